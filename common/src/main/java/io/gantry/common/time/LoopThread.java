@@ -46,7 +46,7 @@ public final class LoopThread implements Timers, AutoCloseable {
     private static void guarded(Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException | AssertionError failure) {
+        } catch (RuntimeException | Error failure) {
             log.atError().setCause(failure).log("task of a loop failed");
         }
     }

@@ -239,7 +239,7 @@ public final class Dispatcher {
                 output = model;
                 observe("OK", null);
                 return model;
-            } catch (RuntimeException | AssertionError problem) {
+            } catch (RuntimeException | Error problem) {
                 Failure failure = failure(problem);
                 String code =
                         api != null && api.hasQueryErrors() ? failure.queryCode() : failure.code();

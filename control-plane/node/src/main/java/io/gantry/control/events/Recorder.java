@@ -63,7 +63,7 @@ final class Recorder implements AutoCloseable {
                     write(closing);
                 }
                 failing = false;
-            } catch (IOException | RuntimeException | AssertionError failure) {
+            } catch (IOException | RuntimeException | Error failure) {
                 giveUp(failure);
             }
         }

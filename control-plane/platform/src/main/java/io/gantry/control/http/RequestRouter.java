@@ -286,7 +286,7 @@ record RequestRouter(
     private static HttpReply reply(Page page) {
         try {
             return page.reply();
-        } catch (RuntimeException | AssertionError failure) {
+        } catch (RuntimeException | Error failure) {
             log.atError().setCause(failure).log("a page failed");
             byte[] text = "internal error\n".getBytes(StandardCharsets.UTF_8);
             return new HttpReply(500, "text/plain", Map.of(), text);

@@ -52,7 +52,7 @@ final class Transfer implements Runnable {
                 }
                 send(endpoint.failure(head, failed));
             }
-        } catch (IOException | RuntimeException failed) {
+        } catch (IOException | RuntimeException | Error failed) {
             log.atLevel(
                             failed instanceof IOException && !(failed instanceof StoreException)
                                     ? Level.DEBUG
@@ -66,7 +66,7 @@ final class Transfer implements Runnable {
     private Reply answer() {
         try {
             return endpoint.answer(head, body);
-        } catch (RuntimeException | AssertionError bug) {
+        } catch (RuntimeException | Error bug) {
             log.atError().setCause(bug).log("a transfer failed");
             return Reply.of(
                     HttpErrors.reply(500, "InternalFailure", "An internal error occurred."));

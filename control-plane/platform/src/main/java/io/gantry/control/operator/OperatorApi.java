@@ -207,7 +207,7 @@ public final class OperatorApi {
             return refusal(OperatorRefused.unavailable(unavailable.sentence()));
         } catch (ServerException unavailable) {
             return refusal(OperatorRefused.unavailable(String.valueOf(unavailable.getMessage())));
-        } catch (RuntimeException | AssertionError failure) {
+        } catch (RuntimeException | Error failure) {
             log.atError().setCause(failure).addKeyValue("path", request.path()).log("call failed");
             return error(500, "ServerException", "An internal error occurred.");
         }

@@ -174,7 +174,7 @@ public final class HttpFront {
     private Reply guarded(Request request) {
         try {
             return answer.apply(request);
-        } catch (RuntimeException | AssertionError failure) {
+        } catch (RuntimeException | Error failure) {
             log.atError().setCause(failure).log("request of a container failed");
             return Reply.message(500, "internal error");
         }

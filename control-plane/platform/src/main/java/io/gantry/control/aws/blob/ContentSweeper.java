@@ -58,7 +58,7 @@ public final class ContentSweeper implements AutoCloseable {
             while (true) {
                 try {
                     sweep();
-                } catch (IOException | RuntimeException | AssertionError failed) {
+                } catch (IOException | RuntimeException | Error failed) {
                     log.atWarn()
                             .setCause(failed)
                             .log("sweeping the object store failed and will be retried");

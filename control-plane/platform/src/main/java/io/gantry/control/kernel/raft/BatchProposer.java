@@ -86,7 +86,7 @@ final class BatchProposer implements Runnable {
                 fail(batch, new LogUnavailable("this node is closing"));
                 Thread.currentThread().interrupt();
                 return;
-            } catch (RuntimeException | AssertionError bug) {
+            } catch (RuntimeException | Error bug) {
                 log.atError().setCause(bug).log("a batch was given up");
                 fail(batch, bug);
             }
@@ -215,7 +215,7 @@ final class BatchProposer implements Runnable {
             for (int i = 0; i < batch.size(); i++) {
                 batch.get(i).done().complete(new Committed(reply.getLogIndex(), replies.get(i)));
             }
-        } catch (RuntimeException | AssertionError bug) {
+        } catch (RuntimeException | Error bug) {
             log.atError().setCause(bug).log("the replies to a batch are lost");
             fail(batch, bug);
         }

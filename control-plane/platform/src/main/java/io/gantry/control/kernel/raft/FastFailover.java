@@ -77,7 +77,7 @@ final class FastFailover {
                 }
                 // A node that has just started helps a follower whose leader has ended.
                 leaderLost.set(id == null && contact.allowsCampaign());
-            } catch (RuntimeException failed) {
+            } catch (RuntimeException | Error failed) {
                 log.atWarn().setCause(failed).log("cannot watch the leader");
             }
             LockSupport.parkNanos(TICK.toNanos());

@@ -115,7 +115,7 @@ public final class Recovery implements AutoCloseable {
         try {
             recovery.read();
             return recovery;
-        } catch (IOException | RuntimeException | AssertionError failed) {
+        } catch (IOException | RuntimeException | Error failed) {
             recovery.close();
             throw failed;
         }

@@ -191,12 +191,12 @@ public final class ReplicaStateMachine extends BaseStateMachine {
         getLifeCycle().transition(LifeCycle.State.STARTING);
         try {
             restore(snapshots.reload());
-        } catch (IOException | RuntimeException | AssertionError damaged) {
-            events.failed(damaged);
-            throw damaged;
+            getLifeCycle().transition(LifeCycle.State.RUNNING);
+            copy.tellRestored();
+        } catch (IOException | RuntimeException | Error failure) {
+            events.failed(failure);
+            throw failure;
         }
-        getLifeCycle().transition(LifeCycle.State.RUNNING);
-        copy.tellRestored();
     }
 
     private void restore(@Nullable SingleFileSnapshotInfo snapshot) throws IOException {
@@ -294,7 +294,7 @@ public final class ReplicaStateMachine extends BaseStateMachine {
             copy.tell(done);
             applyNanos.add(clock.nanoTime() - began);
             return CompletableFuture.completedFuture(new Replies(done.replies()));
-        } catch (RuntimeException | AssertionError bug) {
+        } catch (RuntimeException | Error bug) {
             events.failed(bug);
             // Ratis closes its server when this is thrown.
             throw new IllegalStateException("cannot apply entry " + logged.getIndex(), bug);

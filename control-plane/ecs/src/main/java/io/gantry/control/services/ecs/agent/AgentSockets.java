@@ -84,7 +84,7 @@ public final class AgentSockets {
                                                 scope, action, named(request.getParam(parameter))));
                         T prepared = preparation.prepare(request, agent);
                         context.runOnContext(go -> upgrade(request, prepared, opened, abandoned));
-                    } catch (RuntimeException | AssertionError problem) {
+                    } catch (RuntimeException | Error problem) {
                         UpgradeRefused refusal = refusal(problem);
                         context.runOnContext(go -> refuse(request, refusal));
                     }

@@ -57,7 +57,7 @@ final class Upgrades {
                                                 request,
                                                 peer -> opened.accept(prepared, peer),
                                                 left -> abandoned.accept(prepared)));
-                    } catch (RuntimeException | AssertionError problem) {
+                    } catch (RuntimeException | Error problem) {
                         StreamRefused refusal = refusal(problem);
                         context.runOnContext(go -> refuse(request, refusal));
                     }

@@ -118,7 +118,7 @@ public final class SnapshotTaker implements AutoCloseable {
             measure(state);
             failing = false;
             finished = Math.max(finished, at.getIndex());
-        } catch (IOException | RuntimeException failed) {
+        } catch (IOException | RuntimeException | Error failed) {
             stats = stats.failed();
             retryNanos = clock.nanoTime() + RETRY_NANOS;
             failing = true;

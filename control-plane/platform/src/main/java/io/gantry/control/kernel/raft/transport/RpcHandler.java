@@ -129,7 +129,7 @@ final class RpcHandler extends SimpleChannelInboundHandler<RaftNettyServerReques
             answer.addTo(reply);
         } catch (IOException failed) {
             reply.setExceptionReply(failure(header, failed));
-        } catch (RuntimeException failed) {
+        } catch (RuntimeException | Error failed) {
             log.atWarn().setCause(failed).log("Raft request failed");
             reply.setExceptionReply(failure(header, new IOException(failed.toString())));
         }

@@ -56,7 +56,7 @@ public final class LogMaintenance implements AutoCloseable {
                                 job.run();
                             } catch (InterruptedException closing) {
                                 Thread.currentThread().interrupt();
-                            } catch (IOException | RuntimeException | AssertionError failed) {
+                            } catch (IOException | RuntimeException | Error failed) {
                                 log.atWarn()
                                         .setCause(failed)
                                         .log("log maintenance failed and will be retried");
