@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.common.net.TestPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,19 +17,10 @@ class LocalMembersIT {
     @Test
     void aRejectedReplaceDeletesTheNewNodeOnlyIfItWasNotAdded(@TempDir Path directory)
             throws Exception {
-        var gantry =
-                new GantryScript(
-                        directory,
-                        directory.resolve("home"),
-                        Path.of(System.getProperty("gantry.distribution")),
-                        Path.of(System.getProperty("java.home")));
+        GantryScript gantry = script(directory);
         try {
-            int port = TestPorts.reserve(50);
-            var up =
-                    gantry.run(
-                            "up", "--port=" + port, "--nodes=1", "--workers=1", "--engine=process");
-            assertThat(up.code()).as(up.output()).isZero();
-            assertThat(gantry.run("members", "add", "n2").code()).isZero();
+            up(gantry);
+            assertSucceeds(gantry.run("members", "add", "n2"));
 
             // Below three nodes, the add precedes the removal.
             assertThat(gantry.run("members", "replace", "w1", "n3").output())
@@ -49,5 +42,53 @@ class LocalMembersIT {
         } finally {
             gantry.run("down", "--wipe");
         }
+    }
+
+    @Test
+    void addWaitsForANodeThatTakesMoreThanAMinuteToStart(@TempDir Path directory) throws Exception {
+        GantryScript gantry = script(directory);
+        try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
+            up(gantry);
+            var add = executor.submit(() -> gantry.run("members", "add", "n2"));
+            Path pidFile = gantry.home().resolve("run/n2.pid");
+            while (!Files.exists(pidFile) && !add.isDone()) {
+                Thread.sleep(20);
+            }
+            if (add.isDone()) {
+                assertSucceeds(add.get());
+            }
+            String pid = Files.readString(pidFile).split(" ", -1)[0];
+
+            signal("STOP", pid);
+            Thread.sleep(Duration.ofSeconds(65));
+            signal("CONT", pid);
+
+            assertSucceeds(add.get());
+            assertThat(gantry.run("members", "list").output()).contains("n2");
+        } finally {
+            gantry.run("down", "--wipe");
+        }
+    }
+
+    private static GantryScript script(Path directory) {
+        return new GantryScript(
+                directory,
+                directory.resolve("home"),
+                Path.of(System.getProperty("gantry.distribution")),
+                Path.of(System.getProperty("java.home")));
+    }
+
+    private static void up(GantryScript gantry) throws Exception {
+        String port = "--port=" + TestPorts.reserve(50);
+        assertSucceeds(gantry.run("up", port, "--nodes=1", "--workers=1", "--engine=process"));
+    }
+
+    private static void assertSucceeds(GantryScript.Result result) {
+        assertThat(result.code()).as(result.output()).isZero();
+    }
+
+    private static void signal(String name, String pid) throws Exception {
+        var kill = new ProcessBuilder("sh", "-c", "kill -s %s %s".formatted(name, pid));
+        assertThat(kill.start().waitFor()).isZero();
     }
 }

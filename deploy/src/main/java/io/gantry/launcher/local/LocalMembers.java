@@ -14,7 +14,6 @@ import java.util.function.Consumer;
 
 /** Nodes that come to the installation of this machine, or leave it, with their processes. */
 public final class LocalMembers {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Duration END = Duration.ofSeconds(20);
 
     private final Layout layout;
@@ -133,25 +132,23 @@ public final class LocalMembers {
         installation.saveJoiner(node);
         copyTls(installation.controlPlane().getFirst(), node);
         session.supervisor().start(node);
-        String answer =
-                Patience.await(
-                        LIMIT,
-                        () -> {
-                            if (session.supervisor().find(node) == null) {
-                                throw new Failure(session.supervisor().lastWords(node));
-                            }
-                            NodeStatus status = session.pages().status(node);
-                            // Only then it knows which group it is to be added to.
-                            return status != null && status.applies() ? "waits" : null;
-                        });
-        if (answer == null) {
+        if (!session.supervisor().awaitStart(List.of(node), () -> knowsGroup(session, node))) {
             stop(session, node);
             throw new Failure(
-                    "%s did not find the others within %d s; see %s"
-                            .formatted(id, LIMIT.toSeconds(), layout.log(node)));
+                    "%s did not find the others and made no progress for %d s; see %s"
+                            .formatted(id, StartWait.MAX_STALL.toSeconds(), layout.log(node)));
         }
         progress.done(id + " started, waits to be added");
         return node;
+    }
+
+    /** Whether a starting node knows which group it is to be added to. */
+    private static boolean knowsGroup(Session session, Member node) {
+        if (session.supervisor().find(node) == null) {
+            throw new Failure(session.supervisor().lastWords(node));
+        }
+        NodeStatus status = session.pages().status(node);
+        return status != null && status.applies();
     }
 
     /** A node that was removed ends by itself, but one that hangs shall not stay. */
