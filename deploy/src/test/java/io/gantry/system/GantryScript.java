@@ -1,5 +1,7 @@
 package io.gantry.system;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -75,5 +77,21 @@ public record GantryScript(
             throw new AssertionError(command + " takes too long: " + Files.readString(output));
         }
         return new Result(process.exitValue(), Files.readString(output, StandardCharsets.UTF_8));
+    }
+
+    Path pidFile(String name) {
+        return home.resolve("run").resolve(name + ".pid");
+    }
+
+    /** The ID of the process that has this name now, or had it last. */
+    long pid(String name) throws IOException {
+        return Long.parseLong(Files.readString(pidFile(name)).strip().split("\\s", 2)[0]);
+    }
+
+    /** Sends a signal to a node or worker: KILL, STOP or CONT. */
+    void signal(String name, String signal) throws IOException {
+        String command = "kill -s %s %d".formatted(signal, pid(name));
+        Process kill = new ProcessBuilder("sh", "-c", command).inheritIO().start();
+        assertThat(kill.onExit().join().exitValue()).as("%s (%s)", command, name).isZero();
     }
 }

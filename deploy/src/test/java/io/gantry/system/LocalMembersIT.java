@@ -3,6 +3,7 @@ package io.gantry.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,18 +51,18 @@ class LocalMembersIT {
         try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
             up(gantry);
             var add = executor.submit(() -> gantry.run("members", "add", "n2"));
-            Path pidFile = gantry.home().resolve("run/n2.pid");
-            while (!Files.exists(pidFile) && !add.isDone()) {
-                Thread.sleep(20);
-            }
+            Await.PROCESSES
+                    .everyMillis(20)
+                    .until(
+                            "n2's pid file",
+                            () -> Files.exists(gantry.pidFile("n2")) || add.isDone());
             if (add.isDone()) {
                 assertSucceeds(add.get());
             }
-            String pid = Files.readString(pidFile).split(" ", -1)[0];
 
-            signal("STOP", pid);
+            gantry.signal("n2", "STOP");
             Thread.sleep(Duration.ofSeconds(65));
-            signal("CONT", pid);
+            gantry.signal("n2", "CONT");
 
             assertSucceeds(add.get());
             assertThat(gantry.run("members", "list").output()).contains("n2");
@@ -85,10 +86,5 @@ class LocalMembersIT {
 
     private static void assertSucceeds(GantryScript.Result result) {
         assertThat(result.code()).as(result.output()).isZero();
-    }
-
-    private static void signal(String name, String pid) throws Exception {
-        var kill = new ProcessBuilder("sh", "-c", "kill -s %s %s".formatted(name, pid));
-        assertThat(kill.start().waitFor()).isZero();
     }
 }

@@ -2,7 +2,6 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -169,14 +168,7 @@ final class MultiAzIT {
         assertThat(db.worker(standby)).isNotEqualTo(db.worker(primary));
         String inNetwork = "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' $1) ";
         String successor = db.sh(inNetwork + "hostname -I", standby);
-        String worker =
-                Files.readString(
-                                db.shared
-                                        .gantry
-                                        .home()
-                                        .resolve("run/" + db.worker(primary) + ".pid"))
-                        .strip()
-                        .replaceFirst("(?s)\\s.*", "");
+        String worker = String.valueOf(db.shared.gantry.pid(db.worker(primary)));
         String leader =
                 killsLeader
                         ? db.gantry("status").replaceFirst("(?s).*\n(n\\d) +leader.*", "$1")

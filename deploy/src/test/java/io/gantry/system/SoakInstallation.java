@@ -78,19 +78,12 @@ final class SoakInstallation implements AutoCloseable {
         return file.getProperty(name);
     }
 
-    /** The number of the process that has this name now, or had it last. */
     long pid(String name) throws IOException {
-        String line = Files.readString(home.resolve("run").resolve(name + ".pid"));
-        return Long.parseLong(line.strip().split(" ", 2)[0]);
+        return script.pid(name);
     }
 
-    /** Sends a signal to a process: KILL, STOP or CONT. */
     void signal(String name, String signal) throws IOException {
-        Process kill =
-                new ProcessBuilder("kill", "-s", signal, String.valueOf(pid(name)))
-                        .inheritIO()
-                        .start();
-        assertThat(kill.onExit().join().exitValue()).as("kill -s %s %s", signal, name).isZero();
+        script.signal(name, signal);
     }
 
     private void gantry(String... arguments) throws IOException {
