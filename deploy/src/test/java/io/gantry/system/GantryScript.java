@@ -1,7 +1,9 @@
 package io.gantry.system;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.launcher.local.ProcessId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,7 +15,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The script {@code gantry} as an operator calls it.
+ * The script {@code gantry} as an operator calls it, and the processes that it starts.
  *
  * @param directory where it is called, and where its output goes
  * @param home of the installation
@@ -85,7 +87,7 @@ public record GantryScript(
 
     /** The ID of the process that has this name now, or had it last. */
     long pid(String name) throws IOException {
-        return Long.parseLong(Files.readString(pidFile(name)).strip().split("\\s", 2)[0]);
+        return requireNonNull(ProcessId.parse(Files.readString(pidFile(name)))).pid();
     }
 
     /** Sends a signal to a node or worker: KILL, STOP or CONT. */

@@ -168,13 +168,13 @@ final class MultiAzIT {
         assertThat(db.worker(standby)).isNotEqualTo(db.worker(primary));
         String inNetwork = "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' $1) ";
         String successor = db.sh(inNetwork + "hostname -I", standby);
-        String worker = String.valueOf(db.shared.gantry.pid(db.worker(primary)));
+        String worker = db.worker(primary);
         String leader =
                 killsLeader
                         ? db.gantry("status").replaceFirst("(?s).*\n(n\\d) +leader.*", "$1")
                         : "";
         Instant begun = Instant.now();
-        db.sh("kill -STOP $1", worker);
+        db.shared.gantry.signal(worker, "STOP");
         try {
             db.sh(
                     fault.equals("partition")
@@ -210,7 +210,7 @@ final class MultiAzIT {
                         successor);
             }
         } finally {
-            db.sh("kill -CONT $1", worker);
+            db.shared.gantry.signal(worker, "CONT");
         }
         if (killsLeader) {
             db.gantry("up");
