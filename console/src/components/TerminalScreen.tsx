@@ -22,6 +22,8 @@ function runShell(
     terminal.loadAddon(fit);
     terminal.open(element);
     fit.fit();
+    // The terminal takes the focus without scrolling, and draws nothing while it is off the screen.
+    element.scrollIntoView({ block: "center" });
     terminal.attachCustomKeyEventHandler((event) => !(event.key === "Tab" && event.shiftKey));
 
     const parameters = Object.entries({ tty: "true", columns: `${terminal.cols}`, rows: `${terminal.rows}` });
