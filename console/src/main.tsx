@@ -5,7 +5,7 @@ import "./pages/pages.css";
 import { createTheme, MantineProvider } from "@mantine/core";
 import { QueryClientProvider } from "@tanstack/react-query";
 import { createRoot } from "react-dom/client";
-import { Router } from "wouter";
+import { Router, type AroundNavHandler } from "wouter";
 import { queries } from "./api/queries";
 import { App } from "./shell/App";
 
@@ -20,10 +20,17 @@ const theme = createTheme({
     },
 });
 
+/** Opens another page at its top. For Back and Forward, the browser restores the position. */
+const navigateToTop: AroundNavHandler = (navigate, to, options) => {
+    const from = location.pathname;
+    navigate(to, options);
+    if (location.pathname !== from) scrollTo(0, 0);
+};
+
 createRoot(document.getElementById("root")!).render(
     <MantineProvider theme={theme} defaultColorScheme="auto">
         <QueryClientProvider client={queries}>
-            <Router base="/console">
+            <Router base="/console" aroundNav={navigateToTop}>
                 <App />
             </Router>
         </QueryClientProvider>

@@ -74,3 +74,9 @@ export async function assertAccessible(page) {
         [],
     );
 }
+
+/** Fails unless the whole height of an element is in the window. */
+export async function assertInView(locator) {
+    const { y, height } = await locator.boundingBox();
+    assert.ok(y >= 0 && y + height <= locator.page().viewportSize().height, `${locator} spans ${y} to ${y + height}.`);
+}

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { assertAccessible, aws, openBrowser, signIn } from "./browser.js";
+import { assertAccessible, assertInView, aws, openBrowser, signIn } from "./browser.js";
 
 const NAME = `shop${process.pid}`;
 const SERVER = "echo \"$RELEASE\" >/index.html; /bin/busybox httpd -f -p 8080 -h / & trap 'kill $!' TERM; wait";
@@ -45,7 +45,6 @@ test("a service is created, scaled, deployed blue/green and rolled back by click
 
     await visit("Services");
     await open("Create service");
-    await field("Name").fill("web");
     await field("Cluster").selectOption(NAME);
     await field("Task definition").click();
     await page.getByRole("option", { name: `${NAME}:1` }).click();
@@ -54,6 +53,9 @@ test("a service is created, scaled, deployed blue/green and rolled back by click
     await field("Namespace").fill(`${NAME}.internal`);
     await dialog.getByText("aws elbv2 create-listener").waitFor();
     await field("Subnets").waitFor({ state: "attached" });
+    await press("Create");
+    await assertInView(field("Name").and(page.locator("[aria-invalid=true]")));
+    await field("Name").fill("web");
     await submit("Create");
     try {
         const url = await page

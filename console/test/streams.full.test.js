@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { assertAccessible, aws, openBrowser, signIn } from "./browser.js";
+import { assertAccessible, assertInView, aws, openBrowser, signIn } from "./browser.js";
 
 test("a task's page shows its output as text, and runs a shell in it", async (t) => {
     const { page, problems } = await openBrowser(t);
@@ -21,9 +21,8 @@ test("a task's page shows its output as text, and runs a shell in it", async (t)
 
         await page.getByRole("button", { name: "Open a shell in main" }).click();
         const screen = page.locator(".xterm-rows");
+        await assertInView(screen);
         await screen.getByText(/[#$]/).first().waitFor();
-        const { y, height } = await screen.boundingBox();
-        assert.ok(y >= 0 && y + height <= page.viewportSize().height, `The terminal spans ${y} to ${y + height}.`);
         await page.keyboard.type("echo sum$((20 + 3))\n");
         await screen.getByText("sum23").waitFor();
         await assertAccessible(page);

@@ -1,7 +1,7 @@
 import { Button, Code, CopyButton, Group, Modal, Stack, Text, type ButtonProps } from "@mantine/core";
 import { useDisclosure } from "@mantine/hooks";
 import { useMutation } from "@tanstack/react-query";
-import { createContext, useContext, useRef, type ReactNode } from "react";
+import { createContext, useContext, useEffect, useReducer, useRef, type ReactNode } from "react";
 import { useLocation } from "wouter";
 import { queries } from "../api/queries";
 import { post, region } from "../api/transport";
@@ -73,6 +73,11 @@ export function ActionForm({ steps, submit, destructive, validate, locate, next,
     const [, navigate] = useLocation();
     const done = useRef(new Map<string, unknown>());
     const located = useRef(false);
+    const form = useRef<HTMLFormElement>(null);
+    const [rejections, reject] = useReducer((count: number) => count + 1, 0);
+    useEffect(() => {
+        form.current?.querySelector("[aria-invalid=true]")?.scrollIntoView({ block: "center" });
+    }, [rejections]);
     const run = useMutation({
         mutationFn: async () => {
             const values: Record<string, string> = {};
@@ -84,7 +89,10 @@ export function ActionForm({ steps, submit, destructive, validate, locate, next,
             }
             return values;
         },
-        onError: (error) => (located.current = locate?.(error) ?? false),
+        onError: (error) => {
+            located.current = locate?.(error) ?? false;
+            if (located.current) reject();
+        },
         onSuccess: (values) => {
             close();
             if (next) navigate(next(values));
@@ -94,10 +102,12 @@ export function ActionForm({ steps, submit, destructive, validate, locate, next,
     const script = steps.map((each) => command(each, region)).join("\n");
     return (
         <form
+            ref={form}
             noValidate
             onSubmit={(event) => {
                 event.preventDefault();
                 if (validate?.() ?? true) run.mutate();
+                else reject();
             }}
         >
             <Stack>

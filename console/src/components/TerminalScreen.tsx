@@ -23,7 +23,7 @@ function runShell(
     terminal.open(element);
     fit.fit();
     // The terminal takes the focus without scrolling, and draws nothing while it is off the screen.
-    element.scrollIntoView({ block: "center" });
+    element.scrollIntoView();
     terminal.attachCustomKeyEventHandler((event) => !(event.key === "Tab" && event.shiftKey));
 
     const parameters = Object.entries({ tty: "true", columns: `${terminal.cols}`, rows: `${terminal.rows}` });
@@ -71,7 +71,7 @@ export default function TerminalScreen(props: TerminalProps) {
     return (
         <Stack gap="xs">
             <Box bg={BACKGROUND} p="xs" bdrs="md">
-                <Box ref={screen} h={400} />
+                <Box ref={screen} h={400} style={{ scrollMarginTop: "var(--app-shell-header-height)" }} />
             </Box>
             <Group justify="space-between">
                 <Text size="sm" c="dimmed" role="status">
