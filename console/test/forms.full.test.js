@@ -56,6 +56,10 @@ test("a service is created, scaled, deployed blue/green and rolled back by click
     await press("Create");
     await assertInView(field("Name").and(page.locator("[aria-invalid=true]")));
     await field("Name").fill("web");
+    // A field that is hidden again is not validated.
+    await dialog.getByLabel("Autoscaling").check();
+    await field("Target value").fill("");
+    await dialog.getByLabel("Autoscaling").uncheck();
     await submit("Create");
     try {
         const url = await page

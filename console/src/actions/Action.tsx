@@ -74,7 +74,8 @@ export function ActionForm({ steps, submit, destructive, validate, locate, next,
     const done = useRef(new Map<string, unknown>());
     const located = useRef(false);
     const form = useRef<HTMLFormElement>(null);
-    const [rejections, reject] = useReducer((count: number) => count + 1, 0);
+    // A counter, so that the scroll follows the rendering of the errors.
+    const [rejections, showInvalidField] = useReducer((count: number) => count + 1, 0);
     useEffect(() => {
         form.current?.querySelector("[aria-invalid=true]")?.scrollIntoView({ block: "center" });
     }, [rejections]);
@@ -91,7 +92,7 @@ export function ActionForm({ steps, submit, destructive, validate, locate, next,
         },
         onError: (error) => {
             located.current = locate?.(error) ?? false;
-            if (located.current) reject();
+            if (located.current) showInvalidField();
         },
         onSuccess: (values) => {
             close();
@@ -107,7 +108,7 @@ export function ActionForm({ steps, submit, destructive, validate, locate, next,
             onSubmit={(event) => {
                 event.preventDefault();
                 if (validate?.() ?? true) run.mutate();
-                else reject();
+                else showInvalidField();
             }}
         >
             <Stack>

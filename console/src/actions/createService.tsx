@@ -179,10 +179,12 @@ function ServiceForm({ cluster }: { cluster?: string }) {
         initialValues: { ...initialPlacement(cluster), ...INITIAL },
         validate: {
             ...placementRules,
-            ...scalingRules,
             name: (name) => validName(name.trim()),
             count: validCount,
-            listenerPort: isInRange({ min: 1, max: 65_535 }, "Enter a port."),
+            listenerPort: (port, { balanced }) => balanced && isInRange({ min: 1, max: 65_535 }, "Enter a port.")(port),
+            min: (min, { scaled }) => scaled && scalingRules.min(min),
+            max: (max, values) => values.scaled && scalingRules.max(max, values),
+            target: (target, { scaled }) => scaled && scalingRules.target(target),
         },
     });
     const { values } = form;

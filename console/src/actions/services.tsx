@@ -34,7 +34,10 @@ function DeployForm({ service }: Props) {
             strategy: (present?.strategy ?? "ROLLING") as DeploymentStrategy,
             bake: present?.bakeTimeInMinutes || 5,
         },
-        validate: { bake: isInRange({ min: 0, max: 1_440 }, "Enter 0 to 1,440 minutes.") },
+        validate: {
+            bake: (bake, { strategy }) =>
+                strategy !== "ROLLING" && isInRange({ min: 0, max: 1_440 }, "Enter 0 to 1,440 minutes.")(bake),
+        },
     });
     const { strategy, bake } = form.values;
     const taskDefinition = form.values.definition || shortName(latest?.taskDefinitionArn) || running;
