@@ -22,9 +22,8 @@ const theme = createTheme({
 
 /** Opens another page at its top. For Back and Forward, the browser restores the position. */
 const navigateToTop: AroundNavHandler = (navigate, to, options) => {
-    const from = location.pathname;
     navigate(to, options);
-    if (location.pathname !== from) scrollTo(0, 0);
+    if (!options?.replace) scrollTo(0, 0);
 };
 
 createRoot(document.getElementById("root")!).render(

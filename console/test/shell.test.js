@@ -34,15 +34,15 @@ test("a link signs in once, and the page is live, accessible and self-contained"
     assert.deepEqual(problems, []);
 });
 
-test("a link opens its page at the top, also if that page is cached", async (t) => {
+test("a link opens its page at the top, even if that page is cached", async (t) => {
     const { page } = await openBrowser(t, { viewport: { width: 1280, height: 300 } });
     await signIn(page, "/workers");
     async function visit(name) {
         await page.getByRole("navigation").getByRole("link", { name, exact: true }).click();
         await page.getByRole("heading", { name, level: 1 }).waitFor();
-        await page.waitForFunction("document.documentElement.scrollHeight > innerHeight");
+        await page.waitForFunction(() => globalThis.document.documentElement.scrollHeight > globalThis.innerHeight);
     }
-    await visit("Workers");
+    await visit("Workers"); // Waits for its data to be cached.
     await visit("Overview");
     await page.evaluate("scrollTo(0, document.documentElement.scrollHeight)");
     await visit("Workers");

@@ -92,7 +92,9 @@ export default function Definition() {
                                     allowDeselect={false}
                                     value={String(it.revision)}
                                     onChange={(next) =>
-                                        navigate(path`/definitions/${family}/${next ?? ""}` + location.search)
+                                        navigate(path`/definitions/${family}/${next ?? ""}` + location.search, {
+                                            replace: true,
+                                        })
                                     }
                                 />
                                 <Select
