@@ -56,10 +56,6 @@ test("a service is created, scaled, deployed blue/green and rolled back by click
     await press("Create");
     await assertInView(field("Name").and(page.locator("[aria-invalid=true]")));
     await field("Name").fill("web");
-    // A field that is hidden again is not validated.
-    await dialog.getByLabel("Autoscaling").check();
-    await field("Target value").fill("");
-    await dialog.getByLabel("Autoscaling").uncheck();
     await submit("Create");
     try {
         const url = await page
@@ -102,4 +98,41 @@ test("a service is created, scaled, deployed blue/green and rolled back by click
         const region = "ap-southeast-3";
         await aws(page, "ecs", "deleteService", { cluster: NAME, service: "web", force: true }, undefined, region);
     }
+});
+
+test("only visible fields keep a service from being created, and they say why", async (t) => {
+    const { page } = await openBrowser(t);
+    const dialog = page.getByRole("dialog");
+    const field = (label) => dialog.getByLabel(label, { exact: true }).first();
+    const create = () => dialog.getByRole("button", { name: "Create", exact: true }).click();
+    await signIn(page, "/services");
+    await aws(page, "ecs", "registerTaskDefinition", {
+        family: NAME,
+        containerDefinitions: [{ name: "main", image: "gantry-sample:latest", memory: 32 }],
+    });
+    await page.route(/describeTaskDefinition/, (route) => route.abort());
+    await page.getByRole("button", { name: "Create service" }).first().click();
+    await field("Name").fill(NAME);
+    await field("Tasks").fill("0");
+    await field("Cluster").selectOption("default");
+    await field("Task definition").click();
+    await page.getByRole("option", { name: `${NAME}:1` }).click();
+
+    await dialog.getByLabel("Load balancer").check();
+    await field("Listener port").fill("");
+    const subnets = dialog.locator(".mantine-Pill-remove");
+    await subnets.first().waitFor();
+    while (await subnets.count()) await subnets.first().click();
+    await dialog.getByLabel("Load balancer").uncheck();
+    await dialog.getByLabel("Autoscaling").check();
+    await field("Target value").fill("");
+    await dialog.getByLabel("Autoscaling").uncheck();
+    await create();
+    await dialog.getByText("The definition is still loading, or cannot be read.").waitFor();
+
+    await page.unrouteAll();
+    await dialog.getByText("aws ecs create-service").waitFor();
+    await create();
+    await page.getByRole("heading", { name: NAME, level: 1 }).waitFor();
+    await aws(page, "ecs", "deleteService", { service: NAME });
 });

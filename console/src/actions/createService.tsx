@@ -195,7 +195,11 @@ function ServiceForm({ cluster }: { cluster?: string }) {
     const checkbox = (field: keyof Values) => form.getInputProps(field, { type: "checkbox" });
 
     function validate() {
-        if (form.validate().hasErrors || !placement.definition) return false;
+        if (form.validate().hasErrors) return false;
+        if (!placement.definition) {
+            form.setFieldError("definition", "The definition is still loading, or cannot be read.");
+            return false;
+        }
         if (!values.balanced || portOf(placement)) return true;
         form.setFieldError("definition", "A load balancer needs a definition with a container port.");
         return false;

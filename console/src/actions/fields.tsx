@@ -1,6 +1,7 @@
 import { MultiSelect, NativeSelect, Select, SimpleGrid, type SelectProps } from "@mantine/core";
 import { matches, type UseFormReturnType } from "@mantine/form";
 import { useQuery } from "@tanstack/react-query";
+import { useEffect } from "react";
 import { allPages, call } from "../api/calls";
 import { useCall } from "../api/queries";
 import { shortName } from "../components/format";
@@ -108,6 +109,10 @@ export function PlacementFields<V extends Placement>({
     network?: boolean;
 }) {
     const form = own as unknown as UseFormReturnType<Placement>;
+    // An empty choice that is hidden would fail validation without a visible error.
+    useEffect(() => {
+        if (!network && form.values.subnets?.length === 0) form.setFieldValue("subnets", null);
+    }, [network, form]);
     return (
         <>
             <SimpleGrid cols={{ sm: 3 }}>
