@@ -20,7 +20,7 @@ const theme = createTheme({
     },
 });
 
-/** Opens another page at its top. For Back and Forward, the browser restores the position. */
+/** Opens a new history entry at its top; a replaced one keeps its position. */
 const navigateToTop: AroundNavHandler = (navigate, to, options) => {
     navigate(to, options);
     if (!options?.replace) scrollTo(0, 0);

@@ -93,7 +93,7 @@ export default function Definition() {
                                     value={String(it.revision)}
                                     onChange={(next) =>
                                         navigate(path`/definitions/${family}/${next ?? ""}` + location.search, {
-                                            replace: true,
+                                            replace: true, // Does not scroll to the top.
                                         })
                                     }
                                 />
