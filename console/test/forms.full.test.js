@@ -127,8 +127,10 @@ test("only visible fields keep a service from being created, and they say why", 
     await dialog.getByLabel("Autoscaling").check();
     await field("Target value").fill("");
     await dialog.getByLabel("Autoscaling").uncheck();
-    await create();
-    await dialog.getByText("The definition is still loading, or cannot be read.").waitFor();
+    for (let click = 0; click < 2; click++) {
+        await create();
+        await dialog.getByText("The definition is still loading, or cannot be read.").waitFor();
+    }
 
     await page.unrouteAll();
     await dialog.getByText("aws ecs create-service").waitFor();

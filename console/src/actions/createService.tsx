@@ -197,11 +197,11 @@ function ServiceForm({ cluster }: { cluster?: string }) {
     function validate() {
         if (form.validate().hasErrors) return false;
         if (!placement.definition) {
-            form.setFieldError("definition", "The definition is still loading, or cannot be read.");
+            form.setErrors({ definition: "The definition is still loading, or cannot be read." });
             return false;
         }
         if (!values.balanced || portOf(placement)) return true;
-        form.setFieldError("definition", "A load balancer needs a definition with a container port.");
+        form.setErrors({ definition: "A load balancer needs a definition with a container port." });
         return false;
     }
 
