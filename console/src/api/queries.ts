@@ -1,4 +1,4 @@
-import { QueryClient, useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { QueryClient, useQuery, type UseQueryOptions, type UseQueryResult } from "@tanstack/react-query";
 import { call } from "./calls";
 import type { Input, Operation, Output, ServiceName } from "./models";
 import { ApiError } from "./transport";
@@ -23,8 +23,10 @@ export function useCall<S extends ServiceName, O extends Operation<S>>(
     service: S,
     operation: O,
     input: Input<S, O> | undefined,
+    options?: Pick<UseQueryOptions<Output<S, O>>, "placeholderData">,
 ): UseQueryResult<Output<S, O>> {
     return useQuery({
+        ...options,
         queryKey: [service, operation, input],
         queryFn: () => call(service, operation, input as Input<S, O>),
         enabled: input !== undefined,

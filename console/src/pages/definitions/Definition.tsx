@@ -1,4 +1,4 @@
-import { Group, Select } from "@mantine/core";
+import { Group, Select, Stack } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useLocation, useParams } from "wouter";
 import { RegisterDefinition } from "../../actions";
@@ -37,10 +37,16 @@ export default function Definition() {
     const [, navigate] = useLocation();
     const [other, setOther] = useParam("compare");
     const name = revision ? `${family}:${revision}` : family;
-    const query = useCall("ecs", "describeTaskDefinition", { taskDefinition: name, include: ["TAGS"] });
+    const query = useCall(
+        "ecs",
+        "describeTaskDefinition",
+        { taskDefinition: name, include: ["TAGS"] },
+        // The page keeps its height, and so its scroll position, while another revision loads.
+        { placeholderData: (previous) => (previous?.taskDefinition?.family === family ? previous : undefined) },
+    );
     const base = useCall("ecs", "describeTaskDefinition", other ? { taskDefinition: `${family}:${other}` } : undefined);
     const revisions = useQuery({ queryKey: ["ecs", "revisions", family], queryFn: () => revisionsOf(family) }).data;
-    const definition = query.data?.taskDefinition;
+    const definition = query.isPlaceholderData ? undefined : query.data?.taskDefinition;
     const choice = { size: "xs", w: 130, searchable: true, limit: 100, data: revisions } as const;
     return (
         <Page
@@ -51,7 +57,7 @@ export default function Definition() {
         >
             <Loaded query={query}>
                 {({ taskDefinition: it = {}, tags }) => (
-                    <>
+                    <Stack opacity={query.isPlaceholderData ? 0.4 : undefined} aria-busy={query.isPlaceholderData}>
                         <Section title="Details">
                             <Facts
                                 of={{
@@ -109,7 +115,7 @@ export default function Definition() {
                             {base.error && <Failure error={base.error} />}
                             <Difference of={it} from={base.data?.taskDefinition} />
                         </Section>
-                    </>
+                    </Stack>
                 )}
             </Loaded>
         </Page>
