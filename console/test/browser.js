@@ -75,8 +75,11 @@ export async function assertAccessible(page) {
     );
 }
 
-/** Fails unless the whole height of an element is in the window. */
+/** Fails unless the whole height of an element comes into the window. */
 export async function assertInView(locator) {
-    const { y, height } = await locator.boundingBox();
-    assert.ok(y >= 0 && y + height <= locator.page().viewportSize().height, `${locator} spans ${y} to ${y + height}.`);
+    for (const deadline = Date.now() + TIMEOUT_MILLIS; ; await locator.page().waitForTimeout(100)) {
+        const { y, height } = await locator.boundingBox();
+        if (y >= 0 && y + height <= locator.page().viewportSize().height) return;
+        assert.ok(Date.now() < deadline, `${locator} spans ${y} to ${y + height}.`);
+    }
 }

@@ -4,9 +4,29 @@ import { assertAccessible, assertInView, aws, openBrowser, signIn } from "./brow
 
 const NAME = `shop${process.pid}`;
 const SERVER = "echo \"$RELEASE\" >/index.html; /bin/busybox httpd -f -p 8080 -h / & trap 'kill $!' TERM; wait";
+const DENIED = "The user is not authorized to perform ecs:DescribeTaskDefinition.";
+
+function deny(route) {
+    return route.fulfill({ status: 403, json: { __type: "AccessDeniedException", message: DENIED } });
+}
+
+/** Holds the page's requests for definitions until the returned function is called. */
+async function holdDefinitions(page, answer = (route) => route.continue()) {
+    let release;
+    const released = new Promise((resolve) => (release = resolve));
+    await page.route(/describeTaskDefinition/, (route) => released.then(() => answer(route)));
+    return release;
+}
+
+function register(page, family) {
+    return aws(page, "ecs", "registerTaskDefinition", {
+        family,
+        containerDefinitions: [{ name: "main", image: "gantry-sample:latest", memory: 32 }],
+    });
+}
 
 test("a service is created, scaled, deployed blue/green and rolled back by clicks", async (t) => {
-    const { page, problems } = await openBrowser(t);
+    const { page, problems } = await openBrowser(t, { viewport: { width: 1280, height: 400 } });
     page.setDefaultTimeout(120_000);
     const dialog = page.getByRole("dialog");
     const field = (label) => dialog.getByLabel(label, { exact: true }).first();
@@ -34,7 +54,7 @@ test("a service is created, scaled, deployed blue/green and rolled back by click
     await field("Environment").fill("RELEASE=one");
     await field("Memory").fill("7");
     await press("Register");
-    await field("Memory").and(page.locator("[aria-invalid=true]")).waitFor();
+    await assertInView(field("Memory").and(page.locator("[aria-invalid=true]")));
     await field("Memory").fill("512");
     await submit("Register");
     await open("New revision");
@@ -106,11 +126,8 @@ test("only visible fields keep a service from being created, and they say why", 
     const field = (label) => dialog.getByLabel(label, { exact: true }).first();
     const create = () => dialog.getByRole("button", { name: "Create", exact: true }).click();
     await signIn(page, "/services");
-    await aws(page, "ecs", "registerTaskDefinition", {
-        family: NAME,
-        containerDefinitions: [{ name: "main", image: "gantry-sample:latest", memory: 32 }],
-    });
-    await page.route(/describeTaskDefinition/, (route) => route.abort());
+    await register(page, NAME);
+    await page.route(/describeTaskDefinition/, deny);
     await page.getByRole("button", { name: "Create service" }).first().click();
     await field("Name").fill(NAME);
     await field("Tasks").fill("0");
@@ -127,14 +144,67 @@ test("only visible fields keep a service from being created, and they say why", 
     await dialog.getByLabel("Autoscaling").check();
     await field("Target value").fill("");
     await dialog.getByLabel("Autoscaling").uncheck();
-    for (let click = 0; click < 2; click++) {
-        await create();
-        await dialog.getByText("The definition is still loading, or cannot be read.").waitFor();
-    }
+    await create();
+    await dialog.getByText(DENIED).waitFor();
+    // The error also shows during the next poll, and after a second click.
+    const release = await holdDefinitions(page);
+    await page.waitForRequest(/describeTaskDefinition/);
+    await create();
+    await dialog.getByText(DENIED).waitFor();
 
-    await page.unrouteAll();
+    release();
     await dialog.getByText("aws ecs create-service").waitFor();
     await create();
     await page.getByRole("heading", { name: NAME, level: 1 }).waitFor();
+
+    await page.getByRole("button", { name: "Deploy", exact: true }).click();
+    await field("Strategy").selectOption("BLUE_GREEN");
+    await field("Bake time").fill("");
+    await field("Strategy").selectOption("ROLLING");
+    await dialog.getByRole("button", { name: "Deploy", exact: true }).click();
+    await dialog.waitFor({ state: "hidden" });
     await aws(page, "ecs", "deleteService", { service: NAME });
+});
+
+test("a task is run only after its definition was read or denied", async (t) => {
+    const { page } = await openBrowser(t);
+    const dialog = page.getByRole("dialog");
+    const run = () => dialog.getByRole("button", { name: "Run", exact: true }).click();
+    const family = `${NAME}-run`;
+    await signIn(page, "/clusters/default");
+    await register(page, family);
+    const release = await holdDefinitions(page, deny);
+    await page.getByRole("button", { name: "Run task" }).first().click();
+    await dialog.getByLabel("Task definition", { exact: true }).first().click();
+    await page.getByRole("option", { name: `${family}:1` }).click();
+    await run();
+    const loading = dialog.getByText("The definition is still loading.");
+    await loading.waitFor();
+
+    release();
+    await loading.waitFor({ state: "hidden" });
+    await run();
+    await page.waitForURL(/\/tasks\/default\//);
+    await aws(page, "ecs", "stopTask", { task: page.url().split("/").at(-1) });
+});
+
+test("choosing a revision keeps the scroll position", async (t) => {
+    const { page } = await openBrowser(t, { viewport: { width: 1280, height: 400 } });
+    const family = `${NAME}-revisions`;
+    await signIn(page);
+    await register(page, family);
+    await register(page, family);
+    await page.goto(new URL(`/console/definitions/${family}/2`, page.url()).href);
+    await page.getByLabel("Revision", { exact: true }).first().click();
+    const option = page.getByRole("option", { name: "1", exact: true });
+    await option.hover();
+    const position = await page.evaluate("scrollY");
+    assert.ok(position > 0);
+    const release = await holdDefinitions(page);
+    await option.click();
+    await page.getByRole("heading", { name: `${family}:1`, level: 1 }).waitFor();
+    assert.equal(await page.evaluate("scrollY"), position);
+    release();
+    await page.getByRole("button", { name: "New revision" }).waitFor();
+    assert.equal(await page.evaluate("scrollY"), position);
 });

@@ -196,8 +196,9 @@ function ServiceForm({ cluster }: { cluster?: string }) {
 
     function validate() {
         if (form.validate().hasErrors) return false;
+        // Not setFieldError, which ignores an unchanged message although validate() has just cleared it.
         if (!placement.definition) {
-            form.setErrors({ definition: "The definition is still loading, or cannot be read." });
+            form.setErrors({ definition: placement.problem });
             return false;
         }
         if (!values.balanced || portOf(placement)) return true;

@@ -1,7 +1,8 @@
 import { MultiSelect, NativeSelect, Select, SimpleGrid, type SelectProps } from "@mantine/core";
 import { matches, type UseFormReturnType } from "@mantine/form";
+import { useDidUpdate } from "@mantine/hooks";
 import { useQuery } from "@tanstack/react-query";
-import { useEffect } from "react";
+import { useEffect, useState } from "react";
 import { allPages, call } from "../api/calls";
 import { useCall } from "../api/queries";
 import { shortName } from "../components/format";
@@ -56,14 +57,18 @@ export const placementRules = {
     subnets: (ids: string[] | null) => (ids?.length === 0 ? "Choose a subnet." : null),
 };
 
+function useDefinition(name: string) {
+    const { data, error } = useCall("ecs", "describeTaskDefinition", name ? { taskDefinition: name } : undefined);
+    // A query without data forgets its error during each poll.
+    const [last, setLast] = useState<{ name: string; error: Error }>();
+    if (error && error !== last?.error) setLast({ name, error });
+    return { definition: data?.taskDefinition, failure: last?.name === name ? last.error.message : undefined };
+}
+
 /** Fills in what the user has not chosen: the first cluster, the default VPC and all its subnets. */
 export function usePlacement(values: Placement) {
     const clusters = useCall("ecs", "listClusters", {}).data?.clusterArns?.map(shortName) ?? [];
-    const definition = useCall(
-        "ecs",
-        "describeTaskDefinition",
-        values.definition ? { taskDefinition: values.definition } : undefined,
-    ).data?.taskDefinition;
+    const { definition, failure } = useDefinition(values.definition);
     const vpcs = useCall("ec2", "describeVpcs", {}).data?.Vpcs ?? [];
     const vpc = vpcs.find((each) => (values.vpc ? each.VpcId === values.vpc : each.IsDefault)) ?? vpcs[0];
     const inVpc = vpc && { Filters: [{ Name: "vpc-id", Values: [vpc.VpcId ?? ""] }] };
@@ -78,6 +83,9 @@ export function usePlacement(values: Placement) {
     return {
         clusters,
         definition,
+        unreadable: failure !== undefined,
+        /** Why there is no definition. */
+        problem: definition ? undefined : (failure ?? "The definition is still loading."),
         vpcs,
         vpc,
         allSubnets,
@@ -113,6 +121,7 @@ export function PlacementFields<V extends Placement>({
     useEffect(() => {
         if (!network && form.values.subnets?.length === 0) form.setFieldValue("subnets", null);
     }, [network, form]);
+    useDidUpdate(() => form.clearFieldError("definition"), [of.problem]);
     return (
         <>
             <SimpleGrid cols={{ sm: 3 }}>

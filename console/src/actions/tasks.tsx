@@ -26,11 +26,20 @@ function RunForm({ cluster }: { cluster?: string }) {
         },
         ["TASK", "tasks[0].taskArn"],
     );
+
+    function validate() {
+        if (form.validate().hasErrors) return false;
+        // A user may be allowed to run a definition, but not to read it.
+        if (placement.definition || placement.unreadable) return true;
+        form.setErrors({ definition: placement.problem });
+        return false;
+    }
+
     return (
         <ActionForm
             steps={definition ? [run] : []}
             submit="Run"
-            validate={() => !form.validate().hasErrors}
+            validate={validate}
             next={({ TASK }) =>
                 count === 1
                     ? path`/tasks/${placement.cluster}/${shortName(TASK)}`
