@@ -18,8 +18,9 @@ async function holdDefinitions(page, answer = (route) => route.continue()) {
     return release;
 }
 
-function register(page, family) {
+function register(page, family, settings = {}) {
     return aws(page, "ecs", "registerTaskDefinition", {
+        ...settings,
         family,
         containerDefinitions: [{ name: "main", image: "gantry-sample:latest", memory: 32 }],
     });
@@ -166,26 +167,68 @@ test("only visible fields keep a service from being created, and they say why", 
     await aws(page, "ecs", "deleteService", { service: NAME });
 });
 
-test("a task is run only after its definition was read or denied", async (t) => {
-    const { page } = await openBrowser(t);
+/** Submits Run task while the definition loads, and returns the message that this shows. */
+async function runWhileLoading(page, definition) {
     const dialog = page.getByRole("dialog");
-    const run = () => dialog.getByRole("button", { name: "Run", exact: true }).click();
-    const family = `${NAME}-run`;
+    await page.getByRole("button", { name: "Run task" }).first().click();
+    await dialog.getByLabel("Task definition", { exact: true }).first().fill(definition);
+    await page.getByRole("option", { name: definition }).click();
+    await dialog.getByRole("button", { name: "Run", exact: true }).click();
+    const loading = dialog.getByText("The definition is still loading.");
+    await loading.waitFor();
+    return loading;
+}
+
+/** Submits Run task, stops the task and returns it. */
+async function runAndStop(page) {
+    await page.getByRole("dialog").getByRole("button", { name: "Run", exact: true }).click();
+    await page.waitForURL(/\/tasks\/default\//);
+    return (await aws(page, "ecs", "stopTask", { task: page.url().split("/").at(-1) })).task;
+}
+
+test("Run task waits for the definition, which sets the launch type and the network", async (t) => {
+    const { page } = await openBrowser(t);
+    const family = `${NAME}-fargate`;
+    await signIn(page, "/clusters/default");
+    const fargate = { requiresCompatibilities: ["FARGATE"], networkMode: "awsvpc", cpu: "256", memory: "512" };
+    await register(page, family, fargate);
+    const release = await holdDefinitions(page);
+    const loading = await runWhileLoading(page, `${family}:1`);
+    release();
+    await loading.waitFor({ state: "hidden" });
+    await page
+        .getByRole("dialog")
+        .getByText(/subnet-/)
+        .waitFor();
+    assert.equal((await runAndStop(page)).launchType, "FARGATE");
+});
+
+test("a user who may not read a definition can run it", async (t) => {
+    const { page } = await openBrowser(t);
+    const family = `${NAME}-denied`;
     await signIn(page, "/clusters/default");
     await register(page, family);
     const release = await holdDefinitions(page, deny);
-    await page.getByRole("button", { name: "Run task" }).first().click();
-    await dialog.getByLabel("Task definition", { exact: true }).first().click();
-    await page.getByRole("option", { name: `${family}:1` }).click();
-    await run();
-    const loading = dialog.getByText("The definition is still loading.");
-    await loading.waitFor();
+    await runWhileLoading(page, `${family}:1`);
+    release();
+    await page.getByRole("dialog").getByText(DENIED).waitFor();
+    assert.equal((await runAndStop(page)).launchType, "EC2");
+});
 
+test("another error of the definition blocks Run task, and is named even without a message", async (t) => {
+    const { page } = await openBrowser(t);
+    const dialog = page.getByRole("dialog");
+    const family = `${NAME}-failed`;
+    await signIn(page, "/clusters/default");
+    await register(page, family);
+    const json = { __type: "ClientException", message: "" };
+    const release = await holdDefinitions(page, (route) => route.fulfill({ status: 400, json }));
+    const loading = await runWhileLoading(page, `${family}:1`);
     release();
     await loading.waitFor({ state: "hidden" });
-    await run();
-    await page.waitForURL(/\/tasks\/default\//);
-    await aws(page, "ecs", "stopTask", { task: page.url().split("/").at(-1) });
+    await dialog.getByRole("button", { name: "Run", exact: true }).click();
+    await dialog.getByText(/Bad Request|ClientException/).waitFor();
+    assert.deepEqual((await aws(page, "ecs", "listTasks", { family })).taskArns, []);
 });
 
 test("choosing a revision keeps the scroll position", async (t) => {
@@ -204,6 +247,7 @@ test("choosing a revision keeps the scroll position", async (t) => {
     await option.click();
     await page.getByRole("heading", { name: `${family}:1`, level: 1 }).waitFor();
     assert.equal(await page.evaluate("scrollY"), position);
+    assert.equal(await page.getByLabel("Revision", { exact: true }).first().inputValue(), "1");
     release();
     await page.getByRole("button", { name: "New revision" }).waitFor();
     assert.equal(await page.evaluate("scrollY"), position);

@@ -5,6 +5,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useEffect, useState } from "react";
 import { allPages, call } from "../api/calls";
 import { useCall } from "../api/queries";
+import { ApiError } from "../api/transport";
 import { shortName } from "../components/format";
 
 export const validName = matches(/^[\w-]{1,255}$/, "Use 1 to 255 letters, digits, hyphens and underscores.");
@@ -62,7 +63,7 @@ function useDefinition(name: string) {
     // A query without data forgets its error during each poll.
     const [last, setLast] = useState<{ name: string; error: Error }>();
     if (error && error !== last?.error) setLast({ name, error });
-    return { definition: data?.taskDefinition, failure: last?.name === name ? last.error.message : undefined };
+    return { definition: data?.taskDefinition, failure: last?.name === name ? last.error : undefined };
 }
 
 /** Fills in what the user has not chosen: the first cluster, the default VPC and all its subnets. */
@@ -83,9 +84,9 @@ export function usePlacement(values: Placement) {
     return {
         clusters,
         definition,
-        unreadable: failure !== undefined,
+        denied: failure instanceof ApiError && failure.denied,
         /** Why there is no definition. */
-        problem: definition ? undefined : (failure ?? "The definition is still loading."),
+        problem: definition ? undefined : (failure?.message ?? "The definition is still loading."),
         vpcs,
         vpc,
         allSubnets,
@@ -121,7 +122,9 @@ export function PlacementFields<V extends Placement>({
     useEffect(() => {
         if (!network && form.values.subnets?.length === 0) form.setFieldValue("subnets", null);
     }, [network, form]);
-    useDidUpdate(() => form.clearFieldError("definition"), [of.problem]);
+    useDidUpdate(() => {
+        if (form.errors.definition) form.setFieldError("definition", of.problem);
+    }, [of.problem]);
     return (
         <>
             <SimpleGrid cols={{ sm: 3 }}>

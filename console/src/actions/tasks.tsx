@@ -30,7 +30,7 @@ function RunForm({ cluster }: { cluster?: string }) {
     function validate() {
         if (form.validate().hasErrors) return false;
         // A user may be allowed to run a definition, but not to read it.
-        if (placement.definition || placement.unreadable) return true;
+        if (placement.definition || placement.denied) return true;
         form.setErrors({ definition: placement.problem });
         return false;
     }

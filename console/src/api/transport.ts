@@ -74,11 +74,8 @@ async function attempt(url: string, request: RequestInit, timeoutMillis: number)
 
 async function errorOf(response: Response): Promise<ApiError> {
     const error = (await response.json().catch(() => ({}))) as { __type?: string; message?: string };
-    return new ApiError(
-        response.status,
-        error.__type ?? `HTTP ${response.status}`,
-        error.message ?? response.statusText,
-    );
+    const code = error.__type || `HTTP ${response.status}`;
+    return new ApiError(response.status, code, error.message || response.statusText || code);
 }
 
 /**

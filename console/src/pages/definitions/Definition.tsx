@@ -96,7 +96,7 @@ export default function Definition() {
                                     {...choice}
                                     label="Revision"
                                     allowDeselect={false}
-                                    value={String(it.revision)}
+                                    value={revision ?? String(it.revision)}
                                     onChange={(next) =>
                                         navigate(path`/definitions/${family}/${next ?? ""}` + location.search, {
                                             replace: true, // Does not scroll to the top.
