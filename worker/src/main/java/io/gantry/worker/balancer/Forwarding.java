@@ -50,6 +50,7 @@ final class Forwarding {
     private boolean answered;
     private boolean responseEnded;
     private boolean targetCloses;
+    private boolean clientClosed;
 
     private Forwarding(
             Exchange exchange,
@@ -266,7 +267,7 @@ final class Forwarding {
         exchange.touch();
         group.traffic().add(Counter.BYTES, data.length());
         Future<Void> written = to.write(data);
-        if (to.equals(outbound) && !written.isComplete() && to.writeQueueFull()) {
+        if (to.equals(outbound) && !clientClosed && !written.isComplete() && to.writeQueueFull()) {
             request.pause();
             // No drain handler is called after a failed write, or after the response has ended.
             written.onComplete(
@@ -343,10 +344,21 @@ final class Forwarding {
         responseEnded = true;
         if (accepted && !requestEnded) {
             response.closeHandler(null);
+            request.exceptionHandler(_ -> sendQueuedBody());
             exchange.endResponse(null);
         } else {
             exchange.end(null);
         }
+    }
+
+    /**
+     * Vert.x reports the client's close ahead of the body that it has queued. Sends all of that,
+     * and aborts only if it did not complete the request.
+     */
+    private void sendQueuedBody() {
+        clientClosed = true;
+        request.resume();
+        Sockets.afterRead(exchange.client.connection, exchange::abort);
     }
 
     private void finished() {

@@ -73,6 +73,19 @@ final class ConnectionEndTest {
         return sending;
     }
 
+    /** Returns the number of bytes until the connection ends. */
+    private static int readSlowly(Socket socket) throws IOException, InterruptedException {
+        int total = 0;
+        while (true) {
+            int part = socket.getInputStream().readNBytes(64 << 10).length;
+            if (part == 0) {
+                return total;
+            }
+            total += part;
+            Thread.sleep(1);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"1.1", "1.0"})
     void aRejectedUploadGetsTheTargetsResponse(String version) throws Exception {
@@ -111,6 +124,34 @@ final class ConnectionEndTest {
         var sending = send(client, LARGE, true);
         assertThat(target.getInputStream().readAllBytes().length).isEqualTo(LARGE);
         sending.get();
+    }
+
+    /** The sizes vary how much of the body is still queued when the client's close arrives. */
+    @ParameterizedTest
+    @ValueSource(strings = {"keep-alive", "close"})
+    void aSlowTargetThatAcceptedEarlyGetsAllThatAClientSentBeforeItClosed(String connection)
+            throws Exception {
+        for (int size = 6_000_000; size < 7_200_000; size += 100_000) {
+            begin(
+                    Protocol.HTTP,
+                    "POST / HTTP/1.1|Host: a|Connection: %s|Content-Length: %d||"
+                            .formatted(connection, size));
+            write(target, "HTTP/1.1 202 Accepted|Connection: close|Content-Length: 0||");
+            readHead(client);
+            var sending = send(client, size, true);
+            assertThat(readSlowly(target)).isEqualTo(size);
+            sending.get();
+            target.close();
+        }
+    }
+
+    @Test
+    void aTargetThatAcceptedEarlyIsDisconnectedIfTheBodyIsIncomplete() throws Exception {
+        begin(Protocol.HTTP, UPLOAD);
+        write(target, EMPTY);
+        readHead(client);
+        send(client, 1_000, true).get();
+        assertThat(target.getInputStream().readAllBytes()).hasSize(1_000);
     }
 
     @Test
