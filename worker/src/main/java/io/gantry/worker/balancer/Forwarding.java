@@ -50,7 +50,7 @@ final class Forwarding {
     private boolean answered;
     private boolean responseEnded;
     private boolean targetCloses;
-    private boolean clientClosed;
+    private boolean inputStopped;
 
     private Forwarding(
             Exchange exchange,
@@ -267,7 +267,7 @@ final class Forwarding {
         exchange.touch();
         group.traffic().add(Counter.BYTES, data.length());
         Future<Void> written = to.write(data);
-        if (to.equals(outbound) && !clientClosed && !written.isComplete() && to.writeQueueFull()) {
+        if (to.equals(outbound) && !inputStopped && !written.isComplete() && to.writeQueueFull()) {
             request.pause();
             // No drain handler is called after a failed write, or after the response has ended.
             written.onComplete(
@@ -352,11 +352,11 @@ final class Forwarding {
     }
 
     /**
-     * Vert.x reports the client's close ahead of the body that it has queued. Sends all of that,
-     * and aborts only if it did not complete the request.
+     * Vert.x reports the client's close ahead of the body that it has queued. Resuming sends all of
+     * that in a task that runs before the abort, which then affects only an incomplete request.
      */
     private void sendQueuedBody() {
-        clientClosed = true;
+        inputStopped = true;
         request.resume();
         Sockets.afterRead(exchange.client.connection, exchange::abort);
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.net.TestPorts;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -73,15 +74,14 @@ final class ConnectionEndTest {
         return sending;
     }
 
-    /** Returns the number of bytes until the connection ends. */
-    private static int readSlowly(Socket socket) throws IOException, InterruptedException {
-        int total = 0;
+    private static byte[] readSlowly(Socket socket) throws IOException, InterruptedException {
+        var received = new ByteArrayOutputStream();
         while (true) {
-            int part = socket.getInputStream().readNBytes(64 << 10).length;
-            if (part == 0) {
-                return total;
+            byte[] part = socket.getInputStream().readNBytes(64 << 10);
+            if (part.length == 0) {
+                return received.toByteArray();
             }
-            total += part;
+            received.writeBytes(part);
             Thread.sleep(1);
         }
     }
@@ -139,19 +139,29 @@ final class ConnectionEndTest {
             write(target, "HTTP/1.1 202 Accepted|Connection: close|Content-Length: 0||");
             readHead(client);
             var sending = send(client, size, true);
-            assertThat(readSlowly(target)).isEqualTo(size);
+            assertThat(readSlowly(target).length).isEqualTo(size);
             sending.get();
             target.close();
         }
     }
 
-    @Test
-    void aTargetThatAcceptedEarlyIsDisconnectedIfTheBodyIsIncomplete() throws Exception {
-        begin(Protocol.HTTP, UPLOAD);
-        write(target, EMPTY);
-        readHead(client);
-        send(client, 1_000, true).get();
-        assertThat(target.getInputStream().readAllBytes()).hasSize(1_000);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSlowTargetThatAcceptedEarlyGetsALastChunkOnlyIfTheClientSentOne(boolean complete)
+            throws Exception {
+        for (int size = 6_000_000; size < 7_200_000; size += 100_000) {
+            begin(Protocol.HTTP, "POST / HTTP/1.1|Host: a|Transfer-Encoding: chunked||");
+            write(target, "HTTP/1.1 202 Accepted|Connection: close|Content-Length: 0||");
+            readHead(client);
+            var reading = new FutureTask<>(() -> new String(readSlowly(target), ISO_8859_1));
+            Thread.startVirtualThread(reading);
+            write(client, "%x|%s|%s".formatted(size, "x".repeat(size), complete ? "0||" : ""));
+            client.close();
+            assertThat(reading.get().endsWith("\r\n0\r\n\r\n"))
+                    .as("last chunk after %d bytes", size)
+                    .isEqualTo(complete);
+            target.close();
+        }
     }
 
     @Test
