@@ -217,9 +217,7 @@ class LogCheckTest {
     private Path written(Limits limits, int clusters) throws Exception {
         try (var nodes = Nodes.started(directory, 1, limits.withFreeBytes(0))) {
             RaftNode node = nodes.node(nodes.leader());
-            for (int i = 0; i < clusters; i++) {
-                MembershipTest.write(node, "c" + i);
-            }
+            nodes.createClusters(node, clusters);
             int due = clusters / limits.snapshotEntries();
             Await.THREADS.until(
                     "snapshots",

@@ -60,9 +60,7 @@ class MembershipTest {
     void aNewNodeIsSentTheStateWhenTheLogIsGone() throws Exception {
         try (var nodes = Nodes.founded(directory, 1, 2, SMALL)) {
             RaftNode first = nodes.node(nodes.leader());
-            for (int i = 0; i < 400; i++) {
-                write(first, "c" + i);
-            }
+            nodes.createClusters(first, 400);
             Await.THREADS.until("snapshot taken", () -> first.stats().snapshotIndex() > 100);
             RaftNode newcomer = nodes.start(2);
             leader(nodes).add(nodes.peer(2));

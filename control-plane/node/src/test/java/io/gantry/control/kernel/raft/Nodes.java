@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -145,6 +146,18 @@ public final class Nodes implements AutoCloseable {
 
     List<Integer> numbers() {
         return List.copyOf(running.keySet());
+    }
+
+    /**
+     * Creates clusters one by one, and waits for each snapshot that becomes due. A node begins no
+     * snapshot while it writes another, so without the waits their indexes depend on the disk.
+     */
+    void createClusters(RaftNode leader, int count) throws Exception {
+        for (int i = 0; i < count; i++) {
+            var created = leader.submit(RandomCommands.createCluster("c" + i));
+            long due = created.get(10, TimeUnit.SECONDS).index() - limits.snapshotEntries();
+            Await.THREADS.until("due snapshot", () -> leader.stats().snapshotIndex() > due);
+        }
     }
 
     public void crash(int number) {

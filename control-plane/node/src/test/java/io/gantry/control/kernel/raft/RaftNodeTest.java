@@ -176,7 +176,9 @@ class RaftNodeTest {
     void nodesRestartFromSnapshots() throws Exception {
         try (var nodes = Nodes.started(directory, 3, SMALL)) {
             nodes.leader();
-            writeOneByOne(nodes.node(1), "a", 300);
+            for (int i = 0; i < 300; i++) {
+                create(nodes.node(1), "a" + i);
+            }
             for (RaftNode node : nodes.running()) {
                 Await.THREADS.until("snapshot taken", () -> node.stats().snapshotIndex() > 0);
             }
@@ -197,7 +199,7 @@ class RaftNodeTest {
             create(nodes.node(away), "first");
             nodes.crash(away);
             RaftNode leader = nodes.node(nodes.leader());
-            writeOneByOne(leader, "b", 900);
+            nodes.createClusters(leader, 900);
             Await.THREADS.until("log purged", () -> firstLogIndex(nodes, nodes.leader()) > 100);
 
             RaftNode back = nodes.start(away);
@@ -387,12 +389,6 @@ class RaftNodeTest {
 
     private static Committed create(RaftNode node, String name) throws Exception {
         return node.submit(RandomCommands.createCluster(name)).get(10, TimeUnit.SECONDS);
-    }
-
-    private static void writeOneByOne(RaftNode node, String prefix, int count) throws Exception {
-        for (int i = 0; i < count; i++) {
-            create(node, prefix + i);
-        }
     }
 
     private static void assertSame(Collection<RaftNode> nodes) throws Exception {

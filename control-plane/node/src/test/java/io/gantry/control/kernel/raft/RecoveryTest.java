@@ -70,9 +70,7 @@ class RecoveryTest {
     void aSnapshotAndTheLogBehindItAreRecovered() throws Exception {
         try (var nodes = Nodes.founded(directory, 1, 1, SMALL)) {
             RaftNode node = nodes.node(nodes.leader());
-            for (int i = 0; i < 250; i++) {
-                MembershipTest.write(node, "c" + i);
-            }
+            nodes.createClusters(node, 250);
             Await.THREADS.until("snapshot taken", () -> node.stats().snapshotIndex() > 100);
             nodes.crashAll();
             recover(nodes, 1, 250);

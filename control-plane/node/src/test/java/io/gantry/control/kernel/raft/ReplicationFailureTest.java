@@ -99,9 +99,7 @@ class ReplicationFailureTest {
     private void assertAddFailsWithSnapshot(int actualBytes, long expectedBytes) throws Exception {
         try (var nodes = Nodes.founded(directory, 1, 2, SMALL)) {
             RaftNode first = nodes.node(nodes.leader());
-            for (int i = 0; i < 150; i++) {
-                write(first, "c" + i);
-            }
+            nodes.createClusters(first, 150);
             Await.THREADS.until("snapshot taken", () -> first.stats().snapshotIndex() > 0);
             var snapshot = first.group().division().getStateMachine().getLatestSnapshot();
             FileInfo file = snapshot.getFiles().getFirst();
